@@ -17,7 +17,7 @@ public final class LedgerClient {
       System.err.println("Arguments: CLIENT_DIRECTORY NAME [AMOUNT...], with whole amounts");
       System.exit(2);
     }
-    // With TLS, the name in the directory's certificate is the principal instead.
+    // With TLS, the name must be the one in the directory's certificate.
     ClientContext context = ClientContext.load(Path.of(args[0])).name(args[1]);
     try (SynodClient client = SynodClient.connect(context)) {
       for (int i = 2; i < args.length; i++) {
