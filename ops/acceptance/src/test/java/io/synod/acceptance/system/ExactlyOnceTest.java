@@ -43,6 +43,10 @@ class ExactlyOnceTest {
   private static final long KILL_MS = Long.getLong("synod.exactlyOnce.killMs", 1_500);
   private static final int MIN_KILLS = 2;
 
+  /** Without this many replies between two faults, a slow host would only ever restart nodes. */
+  private static final int MIN_REPLIES_BETWEEN_FAULTS = 1_000;
+
+
   private static final long UNITS = 1_000_000_000;
   private static final int PRICE = 100;
   private static final int WINDOW = 64;
@@ -76,6 +80,7 @@ class ExactlyOnceTest {
       offer(client);
       awaitReplies(client, SET_UP_COMMANDS);
       long killNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KILL_MS);
+      long killReplied = 0;
       while (offered <= COMMANDS || kills < MIN_KILLS) {
         if (isOrder(offered + 1)) {
           commands.newOrder(new ClientOrderId().set(offered), Venue.ACME, Side.SELL, PRICE, 1);
@@ -83,9 +88,10 @@ class ExactlyOnceTest {
           commands.setDayEnd(Messages.END_DAY_NOW);
         }
         offer(client);
-        if (System.nanoTime() - killNs >= 0) {
+        if (System.nanoTime() - killNs >= 0 && replied >= killReplied) {
           awaitReplies(client, replied + 1);
           disturb(cluster);
+          killReplied = replied + MIN_REPLIES_BETWEEN_FAULTS;
           killNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KILL_MS);
         }
       }
