@@ -46,7 +46,6 @@ class ExactlyOnceTest {
   /** Without this many replies between two faults, a slow host would only ever restart nodes. */
   private static final int MIN_REPLIES_BETWEEN_FAULTS = 1_000;
 
-
   private static final long UNITS = 1_000_000_000;
   private static final int PRICE = 100;
   private static final int WINDOW = 64;
