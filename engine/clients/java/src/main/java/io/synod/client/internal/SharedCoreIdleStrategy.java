@@ -9,9 +9,9 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * shortest possible time, which lets more threads run than a yield does. One thread uses an
  * instance.
  *
- * <p>Linux schedules the threads of each terminal session or service as a group, and a yield only
- * gives way to the thread's own group. Without the sleep, a node could therefore keep a node of
- * another group off the core for longer than an election timeout.
+ * <p>Linux schedules the threads of each terminal session or service as a group, and a thread only
+ * yields to its own group. Without the sleep, a node could therefore keep a node of another group
+ * off the core for longer than an election timeout.
  *
  * <p>The strategy also yields after several consecutive cycles with work. Otherwise busy threads on
  * one core alternate only at the scheduler's time slice, which lasts milliseconds, while the
