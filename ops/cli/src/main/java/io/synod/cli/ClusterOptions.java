@@ -9,6 +9,7 @@ import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.node.startup.EndpointCheck;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -262,7 +263,14 @@ public sealed class ClusterOptions {
 
   /** Returns the settings file that was given or is implied, or null. */
   public Path config() {
-    return source() == null ? IdentityOption.impliedSettings(spec) : source().config;
+    if (source() == null) {
+      return IdentityOption.impliedSettings(spec);
+    }
+    // A client's directory, such as that of synod dev, stands for its settings file.
+    final Path given = source().config;
+    return given != null && Files.isRegularFile(given.resolve(IdentityOption.SETTINGS_FILE))
+        ? given.resolve(IdentityOption.SETTINGS_FILE)
+        : given;
   }
 
   private Source source() {

@@ -42,7 +42,10 @@ public final class IdentityOption {
           NAME
               + "="
               + given
-              + " is not a directory with a tls.crt: name that of one party, such as operator or client-app inside the directory that synod init has created");
+              + " is not a directory with a tls.crt: name that of one party, such as operator or client-app inside the directory that synod init has created"
+              + (Files.exists(given.resolve(SETTINGS_FILE))
+                  ? ", or give --config=" + given + " instead if the cluster has no TLS"
+                  : ""));
     }
     return given;
   }

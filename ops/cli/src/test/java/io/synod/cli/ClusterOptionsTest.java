@@ -48,6 +48,19 @@ class ClusterOptionsTest {
     assertEquals(8, options.cluster.clusterId(8L));
   }
 
+  @Test
+  void shouldReadTheSettingsInAClientsDirectory() throws IOException {
+    Files.write(
+        directory.resolve(IdentityOption.SETTINGS_FILE),
+        List.of("cluster.id=7", "members=1=a:9000"));
+    assertEquals(List.of(new Endpoint("a", 9000)), ClusterOptions.of(directory).endpoints());
+
+    final Options options = CommandLine.populateCommand(new Options(), "--identity=" + directory);
+    final String message =
+        assertThrows(UserException.class, options.cluster::endpoints).getMessage();
+    assertTrue(message.contains("--config=" + directory), message);
+  }
+
   static final class Options {
     @Mixin ClusterOptions cluster;
     @Mixin IdentityOption identity;

@@ -161,8 +161,9 @@ public final class FeedCommand implements Callable<Integer> {
       err.println("to continue: --history " + feed.historyId() + " --from " + printer.unwritten);
     }
     err.printf(
-        "%d events in %.1f s%s%n",
+        "%d %s in %.1f s%s%n",
         printer.printed,
+        printer.printed == 1 ? "event" : "events",
         (System.nanoTime() - startNs) / 1e9,
         printer.printed == 0
             ? ""

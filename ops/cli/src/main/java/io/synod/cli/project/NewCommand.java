@@ -111,11 +111,12 @@ public final class NewCommand implements Callable<Integer> {
     Arguments.check(
         spec,
         packageName.matches(PACKAGE)
+            && !(packageName + ".").startsWith("java.")
             && Stream.of(packageName.split("\\.", -1)).noneMatch(KEYWORDS::contains),
         "'"
             + packageName
-            + "' is not a Java package: give --package a name without keywords, such as"
-            + " com.acme.risk");
+            + "' is not a Java package: give --package a name without keywords and outside"
+            + " the package java, such as com.acme.risk");
   }
 
   /** A clone of an empty repository counts as empty. */

@@ -94,6 +94,7 @@ class NewCommandTest {
     "my service, --debug, --name",
     "a, --name=<a>, --name",
     "default, --debug, --package",
+    "a, --package=java.util, --package",
     "a, --package=../b, --package"
   })
   void shouldRefuseANameThatWouldNotCompile(
