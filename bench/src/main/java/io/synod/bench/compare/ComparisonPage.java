@@ -97,8 +97,9 @@ final class ComparisonPage {
       report.markdown("### " + setup);
       for (final Pacing load : results.loads(setup)) {
         writeResults(setup, load);
-        LoadPlots.writePercentiles(results, setup, load, report);
-        LoadPlots.writeTimes(results, setup, load, report);
+        final LoadPlots plots = LoadPlots.ofSystems(results, setup, load);
+        plots.writePercentiles(report);
+        plots.writeTimes(report);
       }
     }
   }

@@ -14,49 +14,72 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
-/** Adds the plots of one steady load to a report. Each has a line for every system. */
-final class LoadPlots {
-  private LoadPlots() {}
-
-  /** Plots the latencies of all rounds by their percentile. */
-  static void writePercentiles(
-      final Results results, final Setup setup, final Pacing load, final Report report)
-      throws IOException {
-    final Map<String, Histogram> lines = new LinkedHashMap<>();
+/**
+ * Adds the plots of one steady load to a report.
+ *
+ * @param name the start of the names of the files.
+ * @param conditions what all lines have in common.
+ * @param lines the rounds of each line, by its label.
+ */
+record LoadPlots(String name, Pacing load, String conditions, Map<String, List<LoadResult>> lines) {
+  /** Returns plots with a line for every system that has run in one setup. */
+  static LoadPlots ofSystems(final Results results, final Setup setup, final Pacing load) {
+    final Map<String, List<LoadResult>> lines = new LinkedHashMap<>();
     for (final SystemUnderTest system : results.systems(setup, load)) {
-      final Histogram sum = new Histogram(3);
-      results.of(system, setup, load).forEach(each -> sum.add(each.histogram()));
-      if (sum.getTotalCount() > 0) {
-        lines.put(system.toString(), sum);
-      }
+      lines.put(system.toString(), results.of(system, setup, load));
     }
-    PercentilePlot.write(
-        report.plot(setup.fileName(load) + ".png", "latency by percentile"),
-        Trial.describeLoad(load),
-        setup + ", all rounds",
+    return new LoadPlots(setup.fileName(load), load, setup.toString(), lines);
+  }
+
+  /** Returns plots with a line for every {@link Contender}. */
+  static LoadPlots ofContenders(final Results results, final Pacing load) {
+    final Map<String, List<LoadResult>> lines = new LinkedHashMap<>();
+    for (final Contender each : Contender.values()) {
+      lines.put(each.title, results.of(each.system, each.setup, load));
+    }
+    return new LoadPlots(
+        "defaults-" + Contender.SYNOD.setup.fileName(load),
+        load,
+        Contender.COMMAND_LENGTH + " bytes",
         lines);
   }
 
-  static String timesFile(final Setup setup, final Pacing load) {
-    return setup.fileName(load) + "-time.png";
+  /** Plots the latencies of all rounds by their percentile. */
+  void writePercentiles(final Report report) throws IOException {
+    final Map<String, Histogram> sums = new LinkedHashMap<>();
+    lines.forEach(
+        (label, rounds) -> {
+          final Histogram sum = new Histogram(3);
+          rounds.forEach(each -> sum.add(each.histogram()));
+          if (sum.getTotalCount() > 0) {
+            sums.put(label, sum);
+          }
+        });
+    PercentilePlot.write(
+        report.plot(name + ".png", "latency by percentile"),
+        Trial.describeLoad(load),
+        conditions + ", all rounds",
+        sums);
+  }
+
+  String timesFile() {
+    return name + "-time.png";
   }
 
   /**
    * Plots the p99 against time, which shows whether a system has settled. Each point is the median
    * of one window over all rounds.
    */
-  static void writeTimes(
-      final Results results, final Setup setup, final Pacing load, final Report report)
-      throws IOException {
+  void writeTimes(final Report report) throws IOException {
     final Plot plot =
         new Plot(
-            Trial.describeLoad(load) + ": " + setup,
+            Trial.describeLoad(load) + ": " + conditions,
             "seconds from the start of the measurement; the warm-up precedes it",
             "p99 of each window");
     plot.markX(0);
-    for (final SystemUnderTest system : results.systems(setup, load)) {
+    for (final Map.Entry<String, List<LoadResult>> line : lines.entrySet()) {
       final Map<Double, List<Double>> windows =
-          results.of(system, setup, load).stream()
+          line.getValue().stream()
               .flatMap(each -> each.windows().stream())
               .collect(
                   Collectors.groupingBy(
@@ -65,13 +88,13 @@ final class LoadPlots {
                       Collectors.mapping(Window::p99Us, Collectors.toList())));
       if (!windows.isEmpty()) {
         plot.line(
-            system.toString(),
+            line.getKey(),
             List.copyOf(windows.keySet()),
             windows.values().stream().map(Spread::median).toList());
       }
     }
     if (!plot.isEmpty()) {
-      plot.write(report.plot(timesFile(setup, load), "p99 against time"));
+      plot.write(report.plot(timesFile(), "p99 against time"));
     }
   }
 }

@@ -25,6 +25,9 @@ final class ReadsTrial extends SituationTrial {
   /** Three levels, two sets of nodes, two loads, and each with and without commands. */
   static final int LOADS = 24;
 
+  /** The title of the table without commands. */
+  static final String ALONE = "Reads alone";
+
   private static final int WINDOW = 256;
   private static final long IDLE_POLL_MS = 100;
   private static final String LEASE_MS = "200";
@@ -66,7 +69,7 @@ final class ReadsTrial extends SituationTrial {
   void measure() throws InterruptedException {
     system.pollForLeader();
     try (IdlePoller poller = new IdlePoller(system.connection(), 1, IDLE_POLL_MS)) {
-      measureTable("Reads alone", null);
+      measureTable(ALONE, null);
       poller.checkFailure();
     }
     try (LoadRun writer =
@@ -85,6 +88,10 @@ final class ReadsTrial extends SituationTrial {
     }
   }
 
+  static String row(final ReadConsistency kind, final int nodes) {
+    return kind + " from " + (nodes == 1 ? "the leader" : nodes + " nodes");
+  }
+
   /** Another thread polls the connection. */
   private int awaitLeader() throws InterruptedException {
     final int[] leader = new int[1];
@@ -101,7 +108,7 @@ final class ReadsTrial extends SituationTrial {
   private void measureRow(
       final String table, final ReadConsistency kind, final List<Integer> ids, final LoadRun writer)
       throws InterruptedException {
-    final String row = kind + " from " + (ids.size() == 1 ? "the leader" : ids.size() + " nodes");
+    final String row = row(kind, ids.size());
     progress(table + ": " + row);
     final long answered = system.sum(Metric.QUERIES_ANSWERED);
     final long leased = system.sum(Metric.LEASE_QUERIES_ANSWERED);

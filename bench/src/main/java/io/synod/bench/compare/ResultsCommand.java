@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     name = "results",
     description = {
       "Regenerates the project's results page, its plots and the README's figures.",
-      "Run it at the top of a Git checkout without changes. It takes about three hours. After an"
+      "Run it at the top of a Git checkout without changes. It takes over two hours. After an"
           + " interruption, run it again: it keeps the trials of the same commit and machine. It"
           + " needs 10 GiB of memory, iproute2, and root or user namespaces."
     })
@@ -93,7 +93,7 @@ public final class ResultsCommand implements Callable<Integer> {
     final JmhSummary jmh = Termination.guard(() -> runJmh(directory.resolve("commit.json")));
     final Report report = new Report(NAME, "Benchmark results", directory, out());
     report.condition("commit", quick ? "unknown; --quick: the results are not reliable" : commit);
-    final Map<String, Object> conditions = commands.get(Study.RATES_ON_DISK).conditions();
+    final Map<String, Object> conditions = commands.get(Study.DEFAULTS).conditions();
     SHARED_CONDITIONS.forEach(name -> report.condition(name, conditions.get(name)));
     new ResultsPage(studies, report).write(jmh, TrialRunner.aborted(saved));
     report.save();

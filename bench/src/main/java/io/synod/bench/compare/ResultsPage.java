@@ -1,7 +1,6 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.jmh.JmhSummary;
-import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Report;
@@ -19,13 +18,14 @@ final class ResultsPage {
       [limitations](../engine/docs/reference/limitations.md#performance) explain where Synod is slow.
 
       Three nodes and the client share the machine's cores. If those are few, that favours Synod, whose \
-      node has one polling thread, over Aeron Cluster, whose node has four. "Synod with TLS" is what \
-      `synod init` creates, and the other systems have no encryption. Bare Aeron sends the messages of a \
+      node has one polling thread, over Aeron Cluster, whose node has four. "Synod with TLS" in the setup \
+      DURABLE is what `synod init` creates. REPLICATED means without fsync, which is Aeron Cluster's \
+      default. The other systems have no encryption. Bare Aeron sends the messages of a \
       commit, but has no protocol and no log.
 
       Unless its command says otherwise, a section has three interleaved rounds, in which each load \
       is warmed up for 60 s and then measured for 60 s. A value is the median of the rounds, with their \
-      range in brackets. **Bold** marks a result of a steady load that Synod loses to Aeron Cluster, \
+      range in brackets. **Bold** marks a result of a steady load that Synod loses to Aeron Cluster in the same setup, \
       and [one table](#where-synod-loses) lists all of these. The tables of failovers and large states \
       have rows of ratios instead, in which Synod's time is the longer one above 1.""";
 
@@ -63,15 +63,11 @@ final class ResultsPage {
       report.markdown(new LoadTable(results).toMarkdown());
       report.markdown(describeNoise(results.all()));
     }
-    for (final Setup setup : results.setups()) {
-      for (final Pacing load : results.loads(setup)) {
-        switch (study) {
-          case RATES_ON_DISK, RATES_IN_MEMORY -> LoadPlots.writeTimes(results, setup, load, report);
-          case CLOSED_LOOPS -> LoadPlots.writePercentiles(results, setup, load, report);
-          default -> {
-            // The comparison's own report has the plots of all loads.
-          }
-        }
+    for (final LoadPlots plots : plots(study, results)) {
+      if (plots.load().isOpen()) {
+        plots.writeTimes(report);
+      } else {
+        plots.writePercentiles(report);
       }
     }
     for (final SituationSection section : results.sections()) {
@@ -79,6 +75,21 @@ final class ResultsPage {
         section.writeResults(report);
       }
     }
+  }
+
+  /** The comparison's own report has the plots of all loads. */
+  private static List<LoadPlots> plots(final Study study, final Results results) {
+    return switch (study) {
+      case DEFAULTS ->
+          results.loads(Contender.SYNOD.setup).stream()
+              .map(load -> LoadPlots.ofContenders(results, load))
+              .toList();
+      case RATES_IN_MEMORY -> {
+        final Setup setup = results.setups().get(0);
+        yield List.of(LoadPlots.ofSystems(results, setup, results.loads(setup).get(0)));
+      }
+      default -> List.of();
+    };
   }
 
   private static String describeNoise(final List<LoadResult> loads) {
