@@ -8,6 +8,7 @@ import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.statemachine.ReplyCache;
 import io.synod.server.internal.statemachine.Timers;
+import io.synod.server.internal.storage.journal.BlockIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +40,6 @@ public final class MemoryBudget {
   private static final long DIRECT_PER_CONNECTION = 2 * KIB;
   private static final long HEAP_PER_INSTANCE = 256;
   private static final long HEAP_PER_SEGMENT = KIB;
-  private static final long LOG_BYTES_PER_INDEX_BYTE = 768;
   private static final long CACHE_BYTES_PER_HEAP_BYTE = 48;
 
   /** The settings that an error message may propose to lower. */
@@ -185,7 +185,8 @@ public final class MemoryBudget {
   }
 
   private double indexPerLogByte() {
-    return 1.0 / LOG_BYTES_PER_INDEX_BYTE + (double) HEAP_PER_SEGMENT / config.segmentLength();
+    return 1.0 / BlockIndex.LOG_BYTES_PER_INDEX_BYTE
+        + (double) HEAP_PER_SEGMENT / config.segmentLength();
   }
 
   /** Lists the items and each single change of a setting that fits. The JVM option follows. */

@@ -7,13 +7,16 @@ import org.agrona.collections.Hashing;
  * A sparse in-memory index from instances to their approximate location in one segment. The segment
  * is divided into blocks of {@link #BLOCK_LENGTH} bytes. For each block, the index stores the
  * lowest and highest instance of the records that start in it. Groups of blocks are summarized in
- * the same way, so a search skips most blocks. The index takes 53 bytes per block.
+ * the same way, so a search skips most blocks.
  *
  * <p>Each block and group has two ranges. A node that is catching up interleaves old, fetched
  * instances with new ones. A single range would span both, and a lookup of any instance in between
  * would search nearly every block.
  */
 public final class BlockIndex {
+  /** The index takes a little under 49 bytes of heap for each block. */
+  public static final int LOG_BYTES_PER_INDEX_BYTE = 672;
+
   /** Length of a block in bytes. */
   static final int BLOCK_LENGTH = 32 * 1024;
 

@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -15,6 +16,22 @@ class BlockIndexTest {
   private final BlockIndex index = new BlockIndex(0);
   private final Map<Long, Integer> newest = new HashMap<>();
   private int offset;
+
+  @Test
+  void shouldTakeNoMoreHeapThanTheMemoryBudgetAssumes() throws IllegalAccessException {
+    final int logBytes = 1 << 30;
+    final BlockIndex full = new BlockIndex(logBytes);
+    long heapBytes = 0;
+    for (final Field field : BlockIndex.class.getDeclaredFields()) {
+      field.setAccessible(true);
+      if (field.get(full) instanceof int[] ints) {
+        heapBytes += (long) Integer.BYTES * ints.length;
+      } else if (field.get(full) instanceof long[] longs) {
+        heapBytes += (long) Long.BYTES * longs.length;
+      }
+    }
+    assertTrue(heapBytes <= logBytes / BlockIndex.LOG_BYTES_PER_INDEX_BYTE, "bytes=" + heapBytes);
+  }
 
   @Test
   void shouldOverlookNoRecordWhateverTheirOrder() {
