@@ -10,11 +10,15 @@ enum Contender {
 
   final String title;
   final SystemUnderTest system;
-  final Setup setup;
+  private final boolean isDurable;
 
   Contender(final String title, final SystemUnderTest system, final boolean isDurable) {
     this.title = title;
     this.system = system;
-    setup = new Setup(isDurable, COMMAND_LENGTH);
+    this.isDurable = isDurable;
+  }
+
+  Setup setup() {
+    return new Setup(isDurable, COMMAND_LENGTH);
   }
 }

@@ -35,10 +35,10 @@ record LoadPlots(String name, Pacing load, String conditions, Map<String, List<L
   static LoadPlots ofContenders(final Results results, final Pacing load) {
     final Map<String, List<LoadResult>> lines = new LinkedHashMap<>();
     for (final Contender each : Contender.values()) {
-      lines.put(each.title, results.of(each.system, each.setup, load));
+      lines.put(each.title, results.of(each.system, each.setup(), load));
     }
     return new LoadPlots(
-        "defaults-" + Contender.SYNOD.setup.fileName(load),
+        "defaults-" + Contender.SYNOD.setup().fileName(load),
         load,
         Contender.COMMAND_LENGTH + " bytes",
         lines);

@@ -31,7 +31,7 @@ final class ReadmeFigures {
   static String of(final Map<Study, Results> studies, final JmhSummary commit) {
     final Results defaults = studies.get(Study.DEFAULTS);
     final List<Pacing> rates =
-        defaults.loads(Contender.SYNOD.setup).stream().filter(Pacing::isOpen).toList();
+        defaults.loads(Contender.SYNOD.setup()).stream().filter(Pacing::isOpen).toList();
     final ReadmeFigures figures = new ReadmeFigures(studies);
     figures.addLoad(FULL_WINDOW, Statistic.THROUGHPUT);
     figures.addLoad(Pacing.closed(256), Statistic.THROUGHPUT);
@@ -59,10 +59,10 @@ final class ReadmeFigures {
     addRow(
         Trial.describeLoad(load) + ": " + join(statistics, Statistic::toString),
         of ->
-            results.hasKeptUp(of.system, of.setup, load)
+            results.hasKeptUp(of.system, of.setup(), load)
                 ? join(
                     statistics,
-                    each -> each.format(results.spread(each, of.system, of.setup, load).median()))
+                    each -> each.format(results.spread(each, of.system, of.setup(), load).median()))
                 : "overloaded");
   }
 
@@ -83,7 +83,7 @@ final class ReadmeFigures {
 
   /** The situations are measured only with fsync. */
   private void addTimes(final String name, final ToDoubleFunction<SystemUnderTest> us) {
-    addRow(name, of -> of.setup.isDurable() ? Durations.format(us.applyAsDouble(of.system)) : "");
+    addRow(name, of -> of.setup().isDurable() ? Durations.format(us.applyAsDouble(of.system)) : "");
   }
 
   private void addRow(final String name, final Function<Contender, String> cell) {
@@ -97,7 +97,7 @@ final class ReadmeFigures {
             .spread(
                 Statistic.THROUGHPUT,
                 SystemUnderTest.ORDER_BOOK,
-                Contender.SYNOD.setup,
+                Contender.SYNOD.setup(),
                 FULL_WINDOW);
     final String row = ReadsTrial.row(ReadConsistency.LINEARIZABLE, 1);
     final Spread reads = samples(Study.READS, Contender.SYNOD.system, ReadsTrial.ALONE, row);

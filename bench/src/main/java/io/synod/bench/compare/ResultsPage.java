@@ -81,7 +81,7 @@ final class ResultsPage {
   private static List<LoadPlots> plots(final Study study, final Results results) {
     return switch (study) {
       case DEFAULTS ->
-          results.loads(Contender.SYNOD.setup).stream()
+          results.loads(Contender.SYNOD.setup()).stream()
               .map(load -> LoadPlots.ofContenders(results, load))
               .toList();
       case RATES_IN_MEMORY -> {
