@@ -16,14 +16,21 @@ import org.agrona.CloseHelper;
  * Polls many {@link SynodClient}s on one thread, as a gateway with a session for each user does.
  * One selector watches all their connections, so only a client that has something to send or to
  * receive makes a system call. This class is not thread-safe, and the same thread must use its
- * clients. Their timers, such as timeouts and tail-loss probes, are checked every 5 ms.
+ * clients. Their timers, such as timeouts and tail-loss probes, are checked every 5 ms. With more
+ * than 250 clients, that interval grows to at most 20 ms.
  *
  * <p>It allocates nothing in the steady state if {@code -XX:AutoBoxCacheMax} exceeds the highest
  * file descriptor, because the JDK's selector boxes those.
  */
 public final class ClientPoller implements AutoCloseable {
-  /** Every client is polled at this interval, for its keep-alives and timeouts. */
-  private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(5);
+  /** A tick polls every client, for its keep-alives and timeouts. */
+  private static final long MIN_TICK_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** A client would take a longer gap for a pause, and prolong its timeouts. */
+  private static final long MAX_TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** An idle client's poll takes microseconds, so a crowd's ticks could fill the whole thread. */
+  private static final long TICK_NS_PER_CLIENT = TimeUnit.MICROSECONDS.toNanos(20);
 
   private final List<Entry> entries = new ArrayList<>();
   private final ArrayDeque<Entry> due = new ArrayDeque<>();
@@ -78,14 +85,14 @@ public final class ClientPoller implements AutoCloseable {
     try {
       SocketWatch.select(selector);
       final long selectedNs = System.nanoTime();
-      if (selectedNs - tickNs >= TICK_NS) {
+      if (selectedNs - tickNs >= tickIntervalNs()) {
         tick();
       }
       // After a slow listener, the next client would miss the input that has arrived meanwhile.
       int work = 0;
       for (int left = due.size(); left > 0; left--) {
         work += due.remove().poll();
-        if (System.nanoTime() - selectedNs >= TICK_NS) {
+        if (System.nanoTime() - selectedNs >= MIN_TICK_NS) {
           return work + 1;
         }
       }
@@ -107,6 +114,10 @@ public final class ClientPoller implements AutoCloseable {
     if (!selector.isOpen()) {
       throw new IllegalStateException("the poller is closed");
     }
+  }
+
+  private long tickIntervalNs() {
+    return Math.max(MIN_TICK_NS, Math.min(MAX_TICK_NS, entries.size() * TICK_NS_PER_CLIENT));
   }
 
   private void tick() {
