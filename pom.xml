@@ -99,7 +99,7 @@
     <jvm.flags.newer></jvm.flags.newer>
 
     <!-- A JUnit tag expression. .github/CONTRIBUTING.md lists the tags. -->
-    <test.tier>!slow</test.tier>
+    <test.tier>!(slow | thorough)</test.tier>
     <!-- For the modules whose default tests may run side by side. Slow tests need the whole machine. -->
     <test.forks>2</test.forks>
     <!-- The default tests are too short for the optimising compiler. -->
@@ -766,6 +766,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds the tests that take a few seconds each, and that may run side by side. -->
+      <id>thorough</id>
+      <properties>
+        <test.tier>!slow</test.tier>
+      </properties>
+    </profile>
     <profile>
       <id>slow</id>
       <properties>

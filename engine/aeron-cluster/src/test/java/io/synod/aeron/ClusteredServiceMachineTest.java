@@ -49,6 +49,7 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -272,6 +273,7 @@ class ClusteredServiceMachineTest {
 
   /** The messages fill more than three terms, and the service never retries after back pressure. */
   @Test
+  @Tag("thorough")
   void shouldCarryALargeSnapshotWithoutBackPressure() {
     final byte[] bytes = new byte[8 << 20];
     new Random(1).nextBytes(bytes);

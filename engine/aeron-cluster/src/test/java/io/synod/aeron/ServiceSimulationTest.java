@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs services on simulated clusters with faults. */
@@ -22,6 +23,7 @@ class ServiceSimulationTest {
   private static final long SEEDS = Long.getLong("synod.test.seeds", 6);
 
   @Test
+  @Tag("thorough")
   void shouldSettleEveryAuctionOnce() {
     Simulation<ClusteredServiceMachine<AuctionHouse>> simulation =
         Simulation.of(() -> ClusteredServiceMachine.forSimulation(AuctionHouse::new));
@@ -34,6 +36,7 @@ class ServiceSimulationTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldCompareTheRepliesOfAServiceThatActsOnItsRole() {
     run(() -> ClusteredServiceMachine.forSimulation(LeadingAuctionHouse::new));
   }
@@ -55,6 +58,7 @@ class ServiceSimulationTest {
 
   /** The nodes have their real roles here, and only the leader's timers count. */
   @Test
+  @Tag("thorough")
   void shouldAgreeIfOnlyTheLeaderSchedulesTimers() {
     final Supplier<AuctionHouse> services =
         () ->
@@ -71,6 +75,7 @@ class ServiceSimulationTest {
 
   /** Each request is the next number of a sequence, so a lost or repeated one shows. */
   @Test
+  @Tag("thorough")
   void shouldDeliverEveryOwnMessageOnceAndInOrder() {
     run(() -> ClusteredServiceMachine.forSimulation(NumberingService::new));
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests detectors that exchange state hashes. A diverged node must detect its own divergence. */
@@ -577,6 +578,7 @@ class DivergenceDetectorTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldNotWaitForEverForATieBreakerThatIsStuck() {
     startAt(3, 1, 2, 3);
     runWithoutThirdHash(310);

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,6 +100,7 @@ class ReconfigurationTest {
     "1, 2, 1 2",
     "1, 2, 2"
   })
+  @Tag("thorough")
   void shouldRecoverIfTheLeaderDiesAtAnyMessageOfAChange(
       final String before, final String added, final String after) {
     boolean isComplete = false;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class VoteRangesTest {
@@ -16,6 +17,7 @@ class VoteRangesTest {
   private final TreeMap<Long, Held> expected = new TreeMap<>();
 
   @Test
+  @Tag("thorough")
   void shouldHoldWhatAMapHoldsWhenRangesOverlapAtRandom() {
     for (int seed = 0; seed < 300; seed++) {
       final SplittableRandom random = new SplittableRandom(seed);

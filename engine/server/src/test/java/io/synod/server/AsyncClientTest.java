@@ -90,6 +90,7 @@ class AsyncClientTest {
 
   /** The first stage closes the port, which the client can only notice in a poll. */
   @Test
+  @Tag("thorough")
   void shouldKeepPollingBetweenTheSlowStagesOfManyTimeouts() throws IOException {
     try (ServerSocket silent = new ServerSocket(0);
         AsyncClient client =

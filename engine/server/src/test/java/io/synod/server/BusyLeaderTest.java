@@ -7,10 +7,12 @@ import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a leader keeps serving other clients while one client saturates it. */
+@Tag("thorough")
 class BusyLeaderTest {
   private static final int BASE_PORT = TestPorts.reserve();
 

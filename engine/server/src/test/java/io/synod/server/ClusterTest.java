@@ -256,6 +256,7 @@ class ClusterTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldApplyBackPressureAndLoseNothingWhenTheWindowIsFull() {
     try (TestCluster cluster =
         new TestCluster(

@@ -6,12 +6,14 @@ import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.NativeMemory;
 import io.synod.test.TestPorts;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node leaves none of OpenSSL's memory to the garbage collector. */
 @Timeout(180)
+@Tag("thorough")
 class NativeResourcesTest {
   private static final int BASE_PORT = TestPorts.reserve();
 

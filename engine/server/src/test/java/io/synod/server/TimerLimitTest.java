@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class TimerLimitTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldRaiseTheLimitByARollingRestart() {
     try (TestCluster cluster = cluster(0, "server", "server", "server")) {
       for (int id = 1; id <= 3; id++) {

@@ -89,6 +89,7 @@ class S3FaultTest {
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "SILENT_CUT", "NO_BODY", "FLIPPED_BIT"})
+  @Tag("thorough")
   void shouldReadEveryKindOfObjectAfterAFaultyTransfer(final Fault fault) throws IOException {
     faults.add(fault);
     try (Archive archive = open()) {
@@ -120,6 +121,7 @@ class S3FaultTest {
 
   /** By default the SDK gives up after four attempts. */
   @Test
+  @Tag("thorough")
   void shouldContinueADownloadThroughAnOutage() {
     try (Archive archive = open()) {
       faults.addAll(List.of(Fault.CUT, Fault.CUT));

@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short command does only the work that it needs, at its start and at its exit. */
+@Tag("thorough")
 class CommandStartTest {
   @TempDir private Path directory;
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ class InstalledNodeTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldFindTheClusterAndTheCertificate() throws Exception {
     final Path settings = etc.resolve("node.properties");
     final Thread node =

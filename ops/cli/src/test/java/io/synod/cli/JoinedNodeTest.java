@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands take a joined node's identity from its data directory. */
+@Tag("thorough")
 class JoinedNodeTest {
   @TempDir private Path directory;
 

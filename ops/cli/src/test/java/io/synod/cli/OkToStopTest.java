@@ -11,12 +11,14 @@ import java.util.Map;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes the Aeron directory from one of three real nodes, which goes on voting. */
 @Timeout(120)
+@Tag("thorough")
 class OkToStopTest {
   private final int port = TestPorts.cluster();
   @TempDir private Path temp;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands with an application that is not on the test's own class path. */
 @Timeout(180)
+@Tag("thorough")
 class UserApplicationTest {
   private static final String MACHINE =
       """

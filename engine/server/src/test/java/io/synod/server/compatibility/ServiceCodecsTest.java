@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class ServiceCodecsTest {
   /** A read outside the message would throw another exception. */
   @ParameterizedTest
   @ValueSource(strings = {"control", "export"})
+  @Tag("thorough")
   void shouldReadOrCleanlyRefuseDamagedMessages(final String schema) {
     final Random random = new Random(47);
     for (final byte[] intact : Samples.of(schema).values()) {

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the reports about state machines that implement only the required methods. */
@@ -103,6 +104,7 @@ class FaultyMachineTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldNameASnapshotThatDoesNotReplaceTheOldState() {
     assertSnapshotIsNamed(
         "does not replace the state",
@@ -143,6 +145,7 @@ class FaultyMachineTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldContinueAfterAnAllowedExceptionAndKeepItsChanges() {
     final String report =
         report(

@@ -12,6 +12,7 @@ import io.synod.test.StatelessMachine;
 import java.time.Duration;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ class FaultyServiceClientTest {
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[1]);
 
   @Test
+  @Tag("thorough")
   void shouldFailOnlyTheCallWhoseCommandThrew() {
     try (LocalCluster cluster = LocalCluster.start(1, FirstByteEcho::new);
         AsyncClient async = AsyncClient.launch(cluster.clientContext());

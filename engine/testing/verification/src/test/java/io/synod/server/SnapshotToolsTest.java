@@ -102,11 +102,13 @@ class SnapshotToolsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("thorough")
   void shouldNameAFlawInTheSimulator(final Flaw flaw) {
     flaw.assertNamedBy(assertThrows(SimulationFailure.class, () -> simulate(flaw::create)));
   }
 
   @Test
+  @Tag("thorough")
   void shouldAcceptAReorderedSnapshotInALocalCluster() {
     try (LocalCluster cluster = LocalCluster.start(3, Sound.HASH_MAP::create)) {
       restartAFollower(cluster);

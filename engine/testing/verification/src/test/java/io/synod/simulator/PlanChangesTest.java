@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class PlanChangesTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldReproduceAShrunkRun() {
     final Simulation<CounterMachine> simulation =
         Simulation.of(CounterMachine::new)

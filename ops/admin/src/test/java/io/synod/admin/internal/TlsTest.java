@@ -43,6 +43,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldGiveAdminPowerOnlyToAnOperatorsCertificate() throws Exception {
     start();
     final SSLContext operator = authority.context(OPERATOR, "olga").sslContext();
@@ -159,6 +161,7 @@ class TlsTest {
 
   /** The threads that handle requests are few, and the probes of a supervisor need them. */
   @Test
+  @Tag("thorough")
   void shouldNotWaitForTheNameServiceWhenItRelays() throws Exception {
     start();
     resources.add(TestDns.install());
@@ -303,6 +306,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldCloseOnlyUnauthenticatedConnectionsAtTheDeadline() throws Exception {
     start();
     final SSLSocket operator = tls(authority.context(OPERATOR, "olga").sslContext());
@@ -320,6 +324,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldRestartTheLimitsAfterEachResponseToACallerWithoutACredential() throws Exception {
     final InetAddress own = InetAddress.getAllByName(NODE_HOST)[0];
     server =

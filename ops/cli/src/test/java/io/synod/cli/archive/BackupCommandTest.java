@@ -114,6 +114,7 @@ class BackupCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldRefuseUnsafeBackupsAndRestores() throws IOException {
     final Path backup = temp.resolve("backup");
     try (SumCluster alone = start(1, "old", true, 1);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class CertCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldLetPartiesInAdjacentStagesOfARotationConnect() throws Exception {
     assertContains("no rotation is in progress", cert(1, "rotate --finish"));
     for (int round = 0; round < 2; round++) {
@@ -106,6 +108,7 @@ class CertCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldRepeatARotationThatLostItsNewKey() throws IOException {
     final TlsContext running = copy("node-1");
     final String key = Files.readString(root.resolve("ca/ca.key"));

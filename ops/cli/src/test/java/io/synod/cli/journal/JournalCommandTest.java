@@ -45,6 +45,7 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -441,6 +442,7 @@ class JournalCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldStartFromTheEarliestStateThatTheHistoryContinues() throws IOException {
     final Path source = directory;
     directory = temp.resolve("compacted");

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,7 @@ class SchemaDecoderTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldPrintValidJsonOrNothingForAnyBytes() {
     final Gson strict = new GsonBuilder().setStrictness(Strictness.STRICT).create();
     final Random random = new Random(1);

@@ -187,6 +187,7 @@ class SupervisedNodeTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldNotWaitForABootstrapIfTheNodeCouldNotStart() throws IOException {
     assertNodeFails("cannot pin node 2", "--set=cpu=1000");
     assertNodeFails("is too small", "--set=journal.max.bytes=100000000000000");

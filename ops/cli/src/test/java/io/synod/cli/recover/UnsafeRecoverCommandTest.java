@@ -46,6 +46,7 @@ class UnsafeRecoverCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldInvalidateEventsThatTheLogMayHaveLost() throws IOException {
     write();
     corruptTheLastVote();

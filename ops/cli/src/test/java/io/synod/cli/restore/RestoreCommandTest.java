@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -253,6 +254,7 @@ class RestoreCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"node", "archive"})
+  @Tag("thorough")
   void shouldKeepTheRevocationsAfterTheRestoredMoment(final String source) {
     assertRestored(20, restore(source, "before", "--to-instance=20"));
     final byte[] change = ConfigurationCodec.encode(revoking(VOTED + 1, -7L));
@@ -453,6 +455,7 @@ class RestoreCommandTest {
             + ANSWER
             + "'|2|states first differ at instance=12 "
       })
+  @Tag("thorough")
   void shouldFindTheFirstCommandAfterWhichTwoReleasesDiffer(
       final String code, final int version, final String expected) throws IOException {
     final CommandRun run =
@@ -498,6 +501,7 @@ class RestoreCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldSeparateRestoredStatesThatHaveGivenTheSameOutput() throws IOException {
     for (final String name : List.of("1", "2")) {
       final Path code = compile("code" + name, "sum.putLong(8, " + name + ");", 1);

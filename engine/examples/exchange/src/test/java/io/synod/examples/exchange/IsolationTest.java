@@ -24,6 +24,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that one account can neither use up the capacity of others nor slow them down. */
@@ -34,6 +35,7 @@ class IsolationTest {
   private static final int MAX_CHAIN = 16;
 
   @Test
+  @Tag("thorough")
   void shouldServeAnAccountAfterOthersHaveUsedUpTheirShares() {
     final Venue venue = new Venue(8 << 20, new NodeContext());
     final Trader victim = venue.open("victim", AccountLimits.ofOpenOrders(800));

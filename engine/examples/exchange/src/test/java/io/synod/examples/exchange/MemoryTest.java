@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +83,7 @@ class MemoryTest {
   /** All allocated bytes together are an upper bound of the retained ones. */
   @ParameterizedTest
   @CsvSource({"1, 1", "1000000, 1", "1000000, 10000"})
+  @Tag("thorough")
   void shouldStayWithinItsDeclaredHeapWhenItIsFull(final int orders, final int ticks) {
     final int instruments = ticks == 1 ? Exchange.MAX_INSTRUMENTS : 16;
     final long[] symbols =
@@ -110,6 +112,7 @@ class MemoryTest {
 
   /** 2 GiB hold the 23.4 million ids of a day if one takes less than 91 bytes. */
   @Test
+  @Tag("thorough")
   void shouldHoldTwoMillionLongIdsOfOneAccountByDefaultAndReuseTheirMemory() {
     final int count = 2_000_000;
     machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);

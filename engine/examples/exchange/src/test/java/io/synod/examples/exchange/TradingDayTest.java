@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that ids and outcomes last exactly for the trading day, also if the pool is full. */
@@ -30,6 +31,7 @@ class TradingDayTest {
   private final Trader bob = venue.open("bob");
 
   @Test
+  @Tag("thorough")
   void shouldRefuseNewIdsAndForgetNoneIfTheShareIsUsedUp() {
     bob.sell("offer", 5, 100);
     ann.buy("filled", 2, 100);
@@ -54,6 +56,7 @@ class TradingDayTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldReduceOrdersBeyondTheShareWithoutTakingTheRoomOfOthers() {
     ann.buy("r0", 100_000, 50);
     ann.buy("partial", 5, 60);
@@ -82,6 +85,7 @@ class TradingDayTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldLetOnlyTheOperatorRaiseTheCapacity() {
     useUpShare(ann);
     assertEquals(100, capacity().usedPercent());
@@ -156,6 +160,7 @@ class TradingDayTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldWarnBeforeEachBound() {
     assertEquals("", warning());
     IntStream.range(0, 1_200).forEach(i -> ann.buy("o" + i, 1, 1));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class BindAddressTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldNotWaitForALookUpThatHangs() {
     final CompletableFuture<Void> end = new CompletableFuture<>();
     final HostNames hanging =

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.agrona.collections.Hashing;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimersTest {
@@ -29,6 +30,7 @@ class TimersTest {
   private final Timers timers = new Timers();
 
   @Test
+  @Tag("thorough")
   void shouldFireByDeadlineThenByIdWhateverWasSetAndCancelledBefore() {
     final Random random = new Random(1);
     final TreeMap<Due, Long> expected = new TreeMap<>(ORDER);

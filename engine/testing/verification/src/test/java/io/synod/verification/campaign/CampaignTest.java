@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class CampaignTest {
 
   @Test
+  @Tag("thorough")
   void shouldReportTheSeedAndContinueIfARunThrows() throws InterruptedException {
     final Campaign campaign =
         new Campaign(
@@ -47,6 +48,7 @@ class CampaignTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldReportTheFirstUnfinishedSeed() throws InterruptedException {
     final CountDownLatch begun = new CountDownLatch(1);
     final CountDownLatch goesOn = new CountDownLatch(1);

@@ -50,6 +50,7 @@ class JazzerTest {
   /** Without this, a change of format could leave a target stuck at the first check. */
   @ParameterizedTest
   @MethodSource("targets")
+  @Tag("thorough")
   void shouldAcceptEverySeed(final String name) throws IOException {
     final FuzzTarget target = Fuzzer.create(name, scratch);
     assertFalse(target.seeds().isEmpty());

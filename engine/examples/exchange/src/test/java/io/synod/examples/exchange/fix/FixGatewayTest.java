@@ -34,6 +34,7 @@ class FixGatewayTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldTradeWithAValidatingClient() throws Exception {
     venue.list("IBM");
     try (FixGateway gateway = start(venue.open());

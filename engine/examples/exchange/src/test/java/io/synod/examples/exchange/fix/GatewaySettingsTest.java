@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class GatewaySettingsTest {
         "[default]|SocketAcceptAddress=:: => set SocketUseSSL=Y",
         "SocketAcceptAddress=0.0.0.0|TlsRequired=false => TlsRequired must be Y or N"
       })
+  @Tag("thorough")
   void shouldRefuseWhatItDoesNotUnderstand(final String lines, final String expected) {
     final String message =
         assertThrows(IllegalArgumentException.class, () -> start(load(PLAIN + lines, UTF_8)))

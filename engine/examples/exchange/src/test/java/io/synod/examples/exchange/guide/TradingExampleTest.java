@@ -12,10 +12,12 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
 import io.synod.testkit.LocalCluster;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
+@Tag("thorough")
 class TradingExampleTest {
   private static final long ACME = Symbols.pack("ACME");
 

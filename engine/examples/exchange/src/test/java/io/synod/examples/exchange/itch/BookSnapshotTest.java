@@ -30,6 +30,7 @@ class BookSnapshotTest {
   private Trader trader;
 
   @Test
+  @Tag("thorough")
   void shouldBeExactWhileASmallBookTurnsOver() {
     open(2_000);
     for (int i = 0; i < 20; i++) {

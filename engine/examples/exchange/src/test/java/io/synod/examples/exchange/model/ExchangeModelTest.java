@@ -1,6 +1,7 @@
 package io.synod.examples.exchange.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -23,13 +24,23 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares every reply, report and ITCH message with those of {@link NaiveExchange}. */
 class ExchangeModelTest {
   private static final long HEAP_BYTES = 16 << 20;
   private static final int COMMANDS_PER_RUN = 1_000;
 
+  /** These seeds have one style each. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 5, 20})
+  void shouldAgreeOnOneRun(final long seed) {
+    assertFalse(new Run(seed).run().events.isEmpty());
+  }
+
   @Test
+  @Tag("thorough")
   void shouldAgreeWithTheNaiveExchange() {
     compare(1, 200);
   }

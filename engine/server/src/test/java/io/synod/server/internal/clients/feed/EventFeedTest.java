@@ -38,6 +38,7 @@ import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -238,6 +239,7 @@ class EventFeedTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldKeepTheEventsThatArePublishedWhileItFetchesEarlierOnes() throws IOException {
     try (ServerSocket silent = new ServerSocket(0);
         EventFeed feed = feed(settingsWith(silent), FreeSpaceProbe.SYSTEM)) {

@@ -127,6 +127,7 @@ class EventQueueTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldIgnoreTheDefaultsOfTheProcess(@TempDir final Path temp) throws Exception {
     final List<String> command =
         ChildJvm.command(UnusualProperties.OPTIONS, FeedChild.class, directory.toString());
@@ -443,6 +444,7 @@ class EventQueueTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldFindEventsThroughEveryIndexWithoutReadingEarlierOnes() throws IOException {
     final int count = 70_000;
     final FeedSettings large = settings(directory, 8 * MAX_BYTES);

@@ -102,6 +102,7 @@ class FeedServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("thorough")
   void shouldSendStoredAndThenLiveEventsOfAnyLength(final boolean hasTls) throws Exception {
     final Node node = start(hasTls);
     publish(node, 1, 3000, 4000);
@@ -127,6 +128,7 @@ class FeedServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("thorough")
   void shouldLeaveANodeThatIsIsolatedOrBehindOrDead(final boolean hasTls) throws Exception {
     final List<Node> all = List.of(start(hasTls), start(hasTls), start(hasTls));
     final TcpProxy proxy =
@@ -282,6 +284,7 @@ class FeedServerTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldServeOthersWhileOnePrincipalHoldsEveryConnectionAndNeverReads() throws Exception {
     final Node node = start(true);
     publish(node, 1, 4000, 4000);
@@ -372,6 +375,7 @@ class FeedServerTest {
 
   /** The first events come in a page, and the later ones are live. */
   @Test
+  @Tag("thorough")
   void shouldReturnFromAPollBetweenTheEventsOfASlowListener() throws Exception {
     final Node node = start(true);
     publish(node, 1, 4, 8);

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ class ForwarderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("thorough")
   void shouldCopyBothWaysAndCloseBothSidesTogether(final boolean hasTls) throws Exception {
     listen(hasTls, ROOMY);
     final SocketStream caller = follower.open(SESSION, 2, client);
@@ -114,6 +116,7 @@ class ForwarderTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldResolveNamesWithoutDelayingOthers() throws Exception {
     listen(false, ROOMY);
     try (TestDns dns = TestDns.install()) {
@@ -173,6 +176,7 @@ class ForwarderTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldNoticeAMemberThatAcceptsButNeverWelcomes() throws Exception {
     listen(false, ROOMY);
     final ServerSocket mute = follower.own(new ServerSocket(0));
@@ -186,6 +190,7 @@ class ForwarderTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldCloseASilentConnectionButNotABusyOne() throws Exception {
     listen(false, new ListenerLimits(16, 16, 4, 600_000, 2_000));
     final SocketStream busy = follower.open(SESSION, 2, null);

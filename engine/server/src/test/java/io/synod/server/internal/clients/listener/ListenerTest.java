@@ -49,6 +49,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +101,7 @@ class ListenerTest {
 
   /** The callers leave, send an invalid record, or stay until the deadline. */
   @Test
+  @Tag("thorough")
   void shouldFreeTheNativeMemoryOfEveryUnfinishedHandshake() throws Exception {
     listen(new ListenerLimits(64, 16, 16, 2000, NEVER));
     Handshakes.assumeOpenSsl(client);
@@ -329,6 +331,7 @@ class ListenerTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("thorough")
   void shouldRefuseARecordThatIsPackedWithKeyUpdates(final Defence defence) throws Exception {
     if (defence == Defence.OPENSSL) {
       listen(ROOMY);

@@ -72,6 +72,7 @@ class SocketStreamTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("thorough")
   void shouldCarryBytesBothWaysAndDeliverThemBeforeTheEnd(final boolean hasTls) throws Exception {
     listen(hasTls);
     final SocketStream caller = port.open(SESSION, 0, client);

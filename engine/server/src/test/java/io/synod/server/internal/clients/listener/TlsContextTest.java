@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,6 +185,7 @@ class TlsContextTest {
 
   /** Uses an intermediate authority, and the key formats that older tools write. */
   @Test
+  @Tag("thorough")
   void shouldAcceptCertificatesFromOpenssl() throws Exception {
     final String script =
         """

@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class ControlServerTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldAnswerDuringAFloodOfSilentCallersAndDropThem() throws IOException {
     for (int i = 0; i < 2 * ControlServer.MAX_CALLERS; i++) {
       connect().write(ByteBuffer.allocate(1), TIMEOUT_MS);

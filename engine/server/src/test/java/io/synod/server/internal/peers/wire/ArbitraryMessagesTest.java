@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -101,6 +102,7 @@ class ArbitraryMessagesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("thorough")
   void shouldSurviveArbitraryMessages(final Start start) {
     int decoded = 0;
     for (int seed = 1; seed <= SEEDS; seed++) {

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -253,6 +254,7 @@ class PeerDecoderTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 20261123})
+  @Tag("thorough")
   void shouldNeverThrowNorPassOnTheImpossibleWhenMessagesAreCorruptedAtRandomBeforeTheChecksum(
       final long seed) {
     final Random random = new Random(seed);

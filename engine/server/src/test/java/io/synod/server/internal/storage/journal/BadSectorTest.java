@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class BadSectorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20_000, 30_000})
+  @Tag("thorough")
   void shouldStartAndKeepTheValuesForWhenTheErrorPasses(final int offset) throws IOException {
     crashAfterSync();
     final Path file = JournalFiles.segments(crashed).get(0);
@@ -96,6 +98,7 @@ class BadSectorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("thorough")
   void shouldTellTheToolsThatTheDiskIsAtFault(final boolean isInHeader) throws IOException {
     try (Journal journal = Held.bootstrap(directory)) {
       append(journal, COUNT);

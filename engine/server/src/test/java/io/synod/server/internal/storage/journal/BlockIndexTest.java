@@ -7,6 +7,7 @@ import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BlockIndexTest {
@@ -34,6 +35,7 @@ class BlockIndexTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldOverlookNoRecordWhateverTheirOrder() {
     final Random random = new Random(5);
     for (int i = 0; i < RECORDS; i++) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.Ballot;
 import io.synod.test.ChildJvm;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ class ChroniclePropertiesTest {
   private static final long MAX_SEGMENT_LENGTH = 1 << 30;
 
   @Test
+  @Tag("thorough")
   void shouldIgnoreTheDefaultsOfTheProcess(@TempDir final Path temp) throws Exception {
     final Path data = temp.resolve("data");
     final String output =

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ class JournalHistoryTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldRecycleTheOldestFilesAndLeaveNoSnapshotWithoutItsLog() throws IOException {
     final long budget = 4 << 20;
     try (Journal journal = open(budget)) {

@@ -34,6 +34,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class JournalReaderTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldFindNoCorruptionDuringConcurrentAppends() throws Exception {
     try (Journal journal = reopen(original, new Held())) {
       final Thread writer =

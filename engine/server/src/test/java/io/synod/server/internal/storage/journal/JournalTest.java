@@ -221,6 +221,7 @@ class JournalTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldFindEveryInstanceWhenSegmentsAreManyAndOrderIsRandom() throws IOException {
     final Path directory = temp.resolve("d");
     final Random random = new Random(5);

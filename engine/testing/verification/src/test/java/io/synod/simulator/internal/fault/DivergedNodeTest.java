@@ -12,11 +12,13 @@ import io.synod.verification.workload.StandardWorkload;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DivergedNodeTest {
   /** Some plans compare no hashes, or choose the node that is down, so the fault skips them. */
   @Test
+  @Tag("thorough")
   void shouldLetANodeThatWasDownReportTheInjectedDivergence() {
     assertTrue(LongStream.rangeClosed(1, 12).filter(this::strikesDuringARestart).count() > 0);
   }

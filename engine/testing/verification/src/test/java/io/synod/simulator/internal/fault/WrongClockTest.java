@@ -11,8 +11,10 @@ import io.synod.verification.workload.StandardWorkload;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class WrongClockTest {
   private final LongSummaryStatistics soundServers = new LongSummaryStatistics();
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.simulator.internal.history.SearchResult.Verdict;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * search's work must grow linearly with the history, both if it is linearizable and if one late
  * reply is wrong.
  */
+@Tag("thorough")
 class LongHistoriesTest {
   private static final int CLIENTS = 4;
   private static final double LOSS = 0.02;

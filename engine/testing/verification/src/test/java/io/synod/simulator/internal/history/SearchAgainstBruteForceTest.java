@@ -9,6 +9,7 @@ import io.synod.verification.workload.KeyValueModel;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the search with the definition of linearizability on many tiny random histories. */
@@ -17,6 +18,7 @@ class SearchAgainstBruteForceTest {
   private static final int MAX_OPERATIONS = 6;
 
   @Test
+  @Tag("thorough")
   void shouldAgreeOnOneKeyWhenHistoriesAreRandom() {
     final String[] commands = {
       "get r",

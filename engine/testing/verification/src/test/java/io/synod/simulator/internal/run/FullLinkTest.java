@@ -11,9 +11,11 @@ import io.synod.simulator.internal.history.Text;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.LongSummaryStatistics;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Five clients keep long commands in flight, and client 0 sends short commands. */
+@Tag("thorough")
 class FullLinkTest {
   private static final int CLIENTS = 6;
   private static final long NS_PER_BYTE = 2_000;

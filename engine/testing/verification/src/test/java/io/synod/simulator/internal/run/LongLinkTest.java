@@ -9,9 +9,11 @@ import io.synod.simulator.internal.cluster.SimulatedStore;
 import io.synod.simulator.internal.history.Text;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.LongSummaryStatistics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Distant nodes, and a client beside their leader. All times are simulated. */
+@Tag("thorough")
 class LongLinkTest {
   private static final long ROUND_TRIP_NS = 20 * MILLISECOND;
 

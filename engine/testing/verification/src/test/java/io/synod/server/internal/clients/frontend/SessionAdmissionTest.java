@@ -10,6 +10,7 @@ import io.synod.server.internal.config.NodeSettings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -272,6 +273,7 @@ class SessionAdmissionTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldExpireNoSessionWhileManyClientsAreStillReconnecting() {
     final List<Client> clients =
         IntStream.range(0, 200).mapToObj(i -> node.admitted(null, i)).toList();
