@@ -25,7 +25,7 @@ jobs:
           - jdk: 17
             command: sudo -E env "PATH=$PATH" .ci/run
           - jdk: 25
-            command: mvn -B verify
+            command: mvn -B verify -Pthorough
     steps:
       - uses: actions/checkout@v4
         with:

@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class RemoteShellTest {
   /** Runs the command on this host, after a greeting such as a login script may print. */
   static final String RSH = "sh -c 'echo welcome; eval \"$2\"' rsh";

@@ -2,8 +2,10 @@ package io.synod.bench.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class RestingOrdersTest {
   @Test
   void shouldFitTheLargestCountIntoTheDefaultExchange() {

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LoadGeneratorTest {
@@ -31,6 +32,7 @@ class LoadGeneratorTest {
 
   /** A lost stop request would look like a cluster that leaves a whole window unanswered. */
   @Test
+  @Tag("thorough")
   void shouldNeverLoseAConcurrentStop() throws InterruptedException {
     for (int i = 0; i < 500; i++) {
       final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.closed(1));

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import javax.imageio.ImageIO;
 import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class LatencyReportTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldDrawEveryReportWhenThereAreSeveral() throws IOException {
     final Path file = directory.resolve("plot.png");
     PercentilePlot.write(

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ class ArchiveTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldKeepTheBenchmarksOutOfLibAndRunThemWithoutJmh() throws Exception {
     final Terminal terminal = new Terminal(directory);
     terminal.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
@@ -110,6 +112,7 @@ class ArchiveTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldRunTheFixGatewayWithLibrariesThatNodesDoNotLoad() throws Exception {
     final Terminal terminal = new Terminal(directory);
     terminal.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");

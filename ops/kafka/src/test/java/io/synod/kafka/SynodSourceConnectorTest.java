@@ -32,6 +32,7 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +113,7 @@ class SynodSourceConnectorTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldCopyEventsAndResumeWithTls() throws InterruptedException {
     final Authoriser authoriser =
         (operation, principal, buffer, offset, length) ->
@@ -154,6 +156,7 @@ class SynodSourceConnectorTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldFailOnLostEventsAndOnAnotherCluster() throws InterruptedException {
     final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =

@@ -59,6 +59,7 @@ class ChaosCommandTest {
   }
 
   @Test
+  @Tag("thorough")
   void shouldSayWhatItNeedsIfToolsAreMissing() throws Exception {
     final Path log = directory.resolve("log");
     final List<String> withoutTools = List.of("env", "PATH=" + directory);

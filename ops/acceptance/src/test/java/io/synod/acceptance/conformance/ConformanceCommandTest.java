@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConformanceCommandTest {
   @Test
+  @Tag("thorough")
   void shouldPassSomeScriptedCasesWithTheJavaClient() {
     final CommandRun run =
         CommandRun.of("conformance", "--only=over-resets|frames-longest|feed-gaps");

@@ -52,12 +52,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The dependency rules of engine/docs/internals/architecture.md. Maven enforces the rules between
  * modules, and these tests enforce the rules within them.
  */
+@Tag("thorough")
 class ArchitectureTest {
   private static final int MAX_CYCLE_SIZE = 5;
 

@@ -19,12 +19,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The public API consists of the packages of eight libraries that have no "internal" in their
  * names.
  */
+@Tag("thorough")
 class PublicApiTest {
   static final Pattern LIBRARY =
       Pattern.compile(

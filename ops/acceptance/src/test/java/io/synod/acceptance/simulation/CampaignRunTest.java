@@ -7,8 +7,10 @@ import io.synod.verification.campaign.Campaign;
 import io.synod.verification.campaign.SeededRuns;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class CampaignRunTest {
   @Test
   void shouldPrintTheCommandThatReproducesEachFailure() {

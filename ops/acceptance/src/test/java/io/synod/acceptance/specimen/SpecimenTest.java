@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Opens every {@link Specimen} with this build. If one of these tests fails, the build has broken
  * its users' data: fix the build, and never the specimen.
  */
+@Tag("thorough")
 class SpecimenTest {
   /** This build precedes release 0.1.0. It has another snapshot layout and records no hashes. */
   private static final String EARLIER_LAYOUT = "b4028def4/replicated";
