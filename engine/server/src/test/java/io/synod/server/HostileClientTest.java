@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node keeps serving other clients whatever an admitted client sends. */
 @Tag("slow")
-@Tag("essential")
 class HostileClientTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int MAX_COMMAND_LENGTH = 64;

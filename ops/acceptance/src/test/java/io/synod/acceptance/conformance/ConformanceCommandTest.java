@@ -27,7 +27,6 @@ class ConformanceCommandTest {
 
   @Test
   @Tag("slow")
-  @Tag("essential")
   void shouldPassEveryCaseWithTheJavaClient() {
     final CommandRun run = CommandRun.of("conformance");
     assertEquals(0, run.exitCode(), run.out());
