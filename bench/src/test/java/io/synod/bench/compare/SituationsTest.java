@@ -93,7 +93,7 @@ class SituationsTest {
   @Tag("benchmarks")
   @Timeout(900)
   void shouldTimeEachInterfaceBesideItsBaselineInOneTable() throws IOException {
-    compare("interfaces", "comparison.md", "--duration=100ms");
+    compare("interfaces", "comparison.md");
 
     final List<Sample> samples = outcomes[0].samples;
     assertEquals(1, samples.stream().map(each -> each.table).distinct().count());
