@@ -55,7 +55,13 @@ class SpecimenTest {
 
   /** Only a durable cluster is promised to survive the reboot of all its hosts. */
   @ParameterizedTest
-  @CsvSource({"0.1.0/durable, true", "0.1.0/replicated, false", EARLIER_LAYOUT + ", false"})
+  @CsvSource({
+    "0.1.0/durable, true",
+    "0.1.0/replicated, false",
+    "0.2.0/durable, true",
+    "0.2.0/replicated, false",
+    EARLIER_LAYOUT + ", false"
+  })
   void shouldContinueTheKilledCluster(final String name, final boolean hasRebooted)
       throws Exception {
     final Specimen specimen = new Specimen(name, directory);
@@ -79,7 +85,14 @@ class SpecimenTest {
 
   /** The full hash covers the bytes of a new snapshot, so it also guards that layout. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0/durable", "0.1.0/replicated", EARLIER_LAYOUT})
+  @ValueSource(
+      strings = {
+        "0.1.0/durable",
+        "0.1.0/replicated",
+        "0.2.0/durable",
+        "0.2.0/replicated",
+        EARLIER_LAYOUT
+      })
   void shouldReplayEverySourceLikeItsRelease(final String name) throws Exception {
     final Specimen specimen = new Specimen(name, directory);
     final List<String> keys = new ArrayList<>(List.of("instance", "state", "stateHash"));
@@ -102,8 +115,9 @@ class SpecimenTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0/durable", EARLIER_LAYOUT})
-  void shouldRestoreTheArchiveAsANewCluster(final String name) throws Exception {
+  @CsvSource({"0.1.0/durable, 1", "0.2.0/durable, 2", EARLIER_LAYOUT + ", 1"})
+  void shouldRestoreTheArchiveAsANewCluster(final String name, final int formatVersion)
+      throws Exception {
     final Specimen specimen = new Specimen(name, directory);
     final String address = TestPorts.endpoint();
     final Path settings = specimen.path("restored.properties");
@@ -123,7 +137,8 @@ class SpecimenTest {
         new Market(each -> new ClientContext().clusterId(1).ingressEndpoints(address).name(each))) {
       assertContents(specimen, market);
     }
-    assertEquals(1, nodes.get(0).membership().join().formatVersion(), "that of the source");
+    assertEquals(
+        formatVersion, nodes.get(0).membership().join().formatVersion(), "that of the source");
   }
 
   private static void assertContents(final Specimen specimen, final Market market)
