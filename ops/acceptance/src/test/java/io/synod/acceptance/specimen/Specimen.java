@@ -91,13 +91,17 @@ final class Specimen {
     return context.wallClock(() -> clockOffsetNs + System.nanoTime());
   }
 
-  /** Sets the boot in which the nodes were killed, so that every host recovers in the same way. */
+  /**
+   * Sets the boot in which the nodes were killed, and forgets their mount, so that every host
+   * recovers in the same way.
+   */
   void bootId(final String bootId) throws IOException {
     for (int id = 1; id <= NODES; id++) {
       final Path manifest = data(id).resolve("manifest");
       final String text =
           Files.readString(manifest)
               .replaceFirst("bootId=.*", "bootId=" + bootId)
+              .replaceFirst("mountId=.*\n", "")
               .replaceFirst("crc32c=.*\n", "");
       final CRC32C crc = new CRC32C();
       crc.update(text.getBytes(US_ASCII));
