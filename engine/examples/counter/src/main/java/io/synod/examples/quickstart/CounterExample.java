@@ -50,7 +50,7 @@ public final class CounterExample {
     try (AsyncClient client = AsyncClient.launch(cluster)) {
       DirectBuffer increment = new UnsafeBuffer(new byte[0]);
       for (int i = 0; i < 5; i++) {
-        DirectBuffer reply = client.call(increment, 0, 0, Duration.ofSeconds(10));
+        DirectBuffer reply = client.call(increment, 0, 0, Duration.ofMinutes(1));
         System.out.println("counter = " + reply.getLong(0));
       }
     } finally {

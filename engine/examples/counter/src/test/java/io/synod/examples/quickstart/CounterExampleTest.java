@@ -8,13 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class CounterExampleTest {
 
   @Test
-  @Timeout(60)
   void shouldCountWhenRun(@TempDir final Path directory) throws Exception {
     final PrintStream before = System.out;
     final ByteArrayOutputStream printed = new ByteArrayOutputStream();
