@@ -1,6 +1,5 @@
 package io.synod.bench.demo;
 
-import com.google.gson.JsonObject;
 import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.process.LoopbackCluster;
@@ -167,7 +166,10 @@ public final class DemoCommand implements Callable<Integer> {
       final LeaderKill kill =
           new LeaderKill(cluster, flow.connection(), options.duration().toMillis() / 2);
       final List<LatencyReport> reports = measure(source, cluster, flow, kill);
-      final String level = level(cluster, flow.awaitLeader(cluster::checkAlive));
+      final int leader = flow.awaitLeader(cluster::checkAlive);
+      final String level =
+          "durability="
+              + RunningDurability.of(cluster.admin(), cluster.endpoint(leader).adminApi());
 
       out.print(System.lineSeparator() + "Commit latency seen by the client (" + level + ")");
       final LatencyReport loaded = reports.get(reports.size() - 1);
@@ -205,13 +207,6 @@ public final class DemoCommand implements Callable<Integer> {
     }
     reports.add(flow.measurePhase(source, pacing, name(pacing), killLeader ? kill : checkAlive));
     return reports;
-  }
-
-  /** A cluster from an earlier run keeps its level, so the settings cannot tell it. */
-  private static String level(final LoopbackCluster cluster, final int node)
-      throws IOException, InterruptedException {
-    final JsonObject status = cluster.admin().get(cluster.endpoint(node).adminApi(), "/v1/status");
-    return "durability=" + status.getAsJsonObject("settings").get("durability").getAsString();
   }
 
   private static String name(final Pacing pacing) {
