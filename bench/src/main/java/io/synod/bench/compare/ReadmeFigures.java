@@ -68,7 +68,7 @@ final class ReadmeFigures {
 
   private void addFailover() {
     addTimes(
-        "the client's wait after the leader is killed",
+        "the client's wait after the leader is killed, with equal timeouts",
         system ->
             samples(Study.FAILOVER, system, FailoverTrial.TITLE, FailoverTrial.KILLED).median());
   }
@@ -101,7 +101,7 @@ final class ReadmeFigures {
                 FULL_WINDOW);
     final String row = ReadsTrial.row(ReadConsistency.LINEARIZABLE, 1);
     final Spread reads = samples(Study.READS, Contender.SYNOD.system, ReadsTrial.ALONE, row);
-    return "With fsync and without TLS, the example exchange commits %s orders a second. With the defaults, the leader answers %s linearizable reads a second."
+    return "With fsync and without TLS, the example exchange commits %s orders a second. With fsync and TLS, the leader answers %s linearizable reads a second."
         .formatted(
             Statistic.THROUGHPUT.format(orders.median()),
             Statistic.THROUGHPUT.format(reads.median()));

@@ -307,9 +307,10 @@ public final class ClientContext {
    * starts at sequence 1. A later command goes to the new session even if its sender has not seen
    * those failures yet. Pushes to the old session are lost.
    *
-   * <p>The client still stops if another client has resumed the session, if the cluster has lost
-   * its commands, if a node refuses a request as too long, or if the session ends before it has
-   * been resumed and its commands replayed.
+   * <p>The client still stops if another client has resumed the session, if the session has lost
+   * commands that were answered, if a node refuses a request as too long, or if the session ends before it has
+   * been resumed and its commands replayed. It cannot tell an expired session from one that an
+   * unsafe recovery or a new bootstrap has lost, so it renews both.
    *
    * @param callback runs on the client's thread after those failures, and before the new session is
    *     opened. It must not block. It may close the client.
