@@ -36,7 +36,8 @@ class ServiceSimulationTest {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("slow")
+  @Tag("simulation")
   void shouldCompareTheRepliesOfAServiceThatActsOnItsRole() {
     run(() -> ClusteredServiceMachine.forSimulation(LeadingAuctionHouse::new));
   }
@@ -58,7 +59,8 @@ class ServiceSimulationTest {
 
   /** The nodes have their real roles here, and only the leader's timers count. */
   @Test
-  @Tag("thorough")
+  @Tag("slow")
+  @Tag("simulation")
   void shouldAgreeIfOnlyTheLeaderSchedulesTimers() {
     final Supplier<AuctionHouse> services =
         () ->
@@ -75,7 +77,8 @@ class ServiceSimulationTest {
 
   /** Each request is the next number of a sequence, so a lost or repeated one shows. */
   @Test
-  @Tag("thorough")
+  @Tag("slow")
+  @Tag("simulation")
   void shouldDeliverEveryOwnMessageOnceAndInOrder() {
     run(() -> ClusteredServiceMachine.forSimulation(NumberingService::new));
   }

@@ -112,7 +112,7 @@ class MemoryTest {
 
   /** 2 GiB hold the 23.4 million ids of a day if one takes less than 91 bytes. */
   @Test
-  @Tag("thorough")
+  @Tag("slow")
   void shouldHoldTwoMillionLongIdsOfOneAccountByDefaultAndReuseTheirMemory() {
     final int count = 2_000_000;
     machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);

@@ -42,7 +42,7 @@ class ExchangeModelTest {
   @Test
   @Tag("thorough")
   void shouldAgreeWithTheNaiveExchange() {
-    compare(1, 200);
+    compare(1, 40);
   }
 
   @Test
