@@ -308,9 +308,9 @@ public final class ClientContext {
    * those failures yet. Pushes to the old session are lost.
    *
    * <p>The client still stops if another client has resumed the session, if the session has lost
-   * commands that were answered, if a node refuses a request as too long, or if the session ends before it has
-   * been resumed and its commands replayed. It cannot tell an expired session from one that an
-   * unsafe recovery or a new bootstrap has lost, so it renews both.
+   * commands that were answered, if a node refuses a request as too long, or if the session ends
+   * before it has been resumed and its commands replayed. It cannot tell an expired session from
+   * one that an unsafe recovery or a new bootstrap has lost, so it renews both.
    *
    * @param callback runs on the client's thread after those failures, and before the new session is
    *     opened. It must not block. It may close the client.
