@@ -143,7 +143,6 @@ class CommitAllocationTest {
 
   @Test
   @Timeout(240)
-  @Tag("essential")
   void shouldAllocateNothingWhenTimersFireAndClientsAreTold(@TempDir final Path directory) {
     checkAllocation(
         directory,

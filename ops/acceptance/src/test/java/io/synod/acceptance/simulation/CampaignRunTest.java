@@ -10,7 +10,8 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("thorough")
+@Tag("slow")
+@Tag("simulation")
 class CampaignRunTest {
   @Test
   void shouldPrintTheCommandThatReproducesEachFailure() {

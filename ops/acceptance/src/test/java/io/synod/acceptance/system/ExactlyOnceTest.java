@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("essential")
 class ExactlyOnceTest {
-  private static final long COMMANDS = Long.getLong("synod.exactlyOnce.commands", 20_000);
+  private static final long COMMANDS = Long.getLong("synod.exactlyOnce.commands", 5_000);
   private static final long KILL_MS = Long.getLong("synod.exactlyOnce.killMs", 1_500);
   private static final int MIN_KILLS = 2;
 

@@ -48,7 +48,8 @@ class CampaignTest {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("slow")
+  @Tag("simulation")
   void shouldReportTheFirstUnfinishedSeed() throws InterruptedException {
     final CountDownLatch begun = new CountDownLatch(1);
     final CountDownLatch goesOn = new CountDownLatch(1);

@@ -14,7 +14,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("thorough")
+@Tag("slow")
+@Tag("simulation")
 class WrongClockTest {
   private final LongSummaryStatistics soundServers = new LongSummaryStatistics();
 

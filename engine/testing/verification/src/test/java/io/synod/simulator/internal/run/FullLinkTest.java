@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Five clients keep long commands in flight, and client 0 sends short commands. */
-@Tag("thorough")
+@Tag("slow")
+@Tag("simulation")
 class FullLinkTest {
   private static final int CLIENTS = 6;
   private static final long NS_PER_BYTE = 2_000;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Distant nodes, and a client beside their leader. All times are simulated. */
-@Tag("thorough")
+@Tag("slow")
+@Tag("simulation")
 class LongLinkTest {
   private static final long ROUND_TRIP_NS = 20 * MILLISECOND;
 
