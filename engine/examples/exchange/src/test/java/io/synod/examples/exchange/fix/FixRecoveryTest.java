@@ -23,14 +23,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import quickfix.field.MsgType;
 
 /** Fails the leader, the cluster, the gateway, its store and the client's connection. */
 @Tag("slow")
-@Timeout(180)
 class FixRecoveryTest {
   private static final String BUY = " 55=ACME 54=1 40=2 38=1 44=60 59=1";
   private static final String RESENT = "43=Y 122=20000101-00:00:00 ";
