@@ -1,11 +1,9 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.bench.run.Market;
-import io.synod.client.SynodClient;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import java.io.PrintWriter;
@@ -38,10 +36,12 @@ final class DemoAccounts {
         out);
   }
 
-  /** Has the operator define the flow's instruments, the maker, the taker and other accounts. */
-  static void define(
-      final LoopbackCluster cluster, final OrderFlow flow, final Map<String, AccountLimits> more) {
-    final AccountLimits maker = flow.limits();
+  /** Defines the instruments and the accounts, and cancels the orders of an earlier load. */
+  static void prepare(
+      final LoopbackCluster cluster,
+      final FlowRun flow,
+      final AccountLimits maker,
+      final Map<String, AccountLimits> more) {
     final Map<String, AccountLimits> accounts = new LinkedHashMap<>(more);
     accounts.put(MAKER, maker);
     // The taker's orders never rest.
@@ -54,9 +54,8 @@ final class DemoAccounts {
             0,
             Long.MAX_VALUE,
             Integer.MAX_VALUE));
-    try (SynodClient operator = SynodClient.connect(cluster.client(ExchangeMachine.OPERATOR))) {
-      new Market(flow).define(operator, accounts);
-    }
+    flow.define(cluster.client(ExchangeMachine.OPERATOR), accounts);
+    flow.clearAccounts();
   }
 
   /** Describes the risk limits in one line. */

@@ -1,6 +1,7 @@
 package io.synod.bench.demo;
 
 import io.synod.bench.load.CommandSupplier;
+import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.HostInfo;
@@ -158,18 +159,14 @@ public final class DemoCommand implements Callable<Integer> {
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describeFlow());
       if (options.hasBooks()) {
-        DemoAccounts.define(cluster, options.flow(), Map.of());
-        flow.clearAccounts();
+        DemoAccounts.prepare(cluster, flow, options.flow().limits(), Map.of());
         out.println(
             "Limits of the maker and the taker: " + DemoAccounts.describe(options.flow().limits()));
       }
       final LeaderKill kill =
           new LeaderKill(cluster, flow.connection(), options.duration().toMillis() / 2);
       final List<LatencyReport> reports = measure(source, cluster, flow, kill);
-      final int leader = flow.awaitLeader(cluster::checkAlive);
-      final String level =
-          "durability="
-              + RunningDurability.of(cluster.admin(), cluster.endpoint(leader).adminApi());
+      final String level = "durability=" + durability(cluster, flow);
 
       out.print(System.lineSeparator() + "Commit latency seen by the client (" + level + ")");
       final LatencyReport loaded = reports.get(reports.size() - 1);
@@ -207,6 +204,15 @@ public final class DemoCommand implements Callable<Integer> {
     }
     reports.add(flow.measurePhase(source, pacing, name(pacing), killLeader ? kill : checkAlive));
     return reports;
+  }
+
+  private static String durability(final LoopbackCluster cluster, final FlowRun flow)
+      throws InterruptedException {
+    final int leader = flow.awaitLeader(cluster::checkAlive);
+    final LoadRun polling = flow.keepAlive();
+    try (polling) {
+      return RunningDurability.of(cluster.admin(), cluster.endpoint(leader).adminApi());
+    }
   }
 
   private static String name(final Pacing pacing) {

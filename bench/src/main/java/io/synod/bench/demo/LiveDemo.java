@@ -77,16 +77,17 @@ final class LiveDemo {
         FlowRun flow = DemoAccounts.connect(cluster, options, out)) {
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describe());
-      DemoAccounts.define(
+      DemoAccounts.prepare(
           cluster,
-          options.flow(),
+          flow,
+          options.flow().limits(),
           hasFix ? Map.of(DemoAccounts.TRADER, DemoGateway.LIMITS) : Map.of());
-      flow.clearAccounts();
       final long symbol = options.flow().instruments().get(0).symbol();
-      try (BookView book = new BookView(cluster.client(DemoAccounts.TAKER), symbol);
+      // The load comes first, because its sessions could expire while the gateway starts.
+      try (LoadRun load = flow.start(source, Idle.BACK_OFF);
+          BookView book = new BookView(cluster.client(DemoAccounts.TAKER), symbol);
           DemoGateway gateway =
-              hasFix ? new DemoGateway(cluster, directory, consolePort + 1) : null;
-          LoadRun load = flow.start(source, Idle.BACK_OFF)) {
+              hasFix ? new DemoGateway(cluster, directory, consolePort + 1) : null) {
         final Failover failover =
             new Failover(cluster, flow.connection(), load.generator(), out::println);
         server.forward(cluster.admin(), cluster.adminApis());

@@ -14,6 +14,7 @@ import io.synod.cli.Terminal;
 import io.synod.cli.UserException;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.examples.exchange.protocol.AccountLimits;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Iterator;
@@ -98,9 +99,35 @@ public final class FlowRun implements AutoCloseable {
     }
   }
 
+  /** Defines the instruments and accounts on the first session. See {@link Market#define}. */
+  void define(final Map<String, AccountLimits> accounts) {
+    market().define(connection().client(), accounts);
+  }
+
+  /** Defines the instruments and accounts on a session of the operator. */
+  public void define(final ClientContext operator, final Map<String, AccountLimits> accounts) {
+    final LoadRun polling = keepAlive();
+    try (polling;
+        SynodClient client = SynodClient.connect(operator)) {
+      new Market(options.flow()).define(client, accounts);
+    }
+  }
+
   /** Prepares the accounts for the order flow. See {@link Market#clear}. */
   public void clearAccounts() {
-    new Market(options.flow()).clear(traders.values());
+    market().clear(traders.values());
+  }
+
+  private Market market() {
+    return new Market(options.flow(), () -> combined.poll(IGNORE_REPLIES));
+  }
+
+  /**
+   * Polls the sessions on another thread until the caller closes the result. They would otherwise
+   * expire while the caller waits for something else.
+   */
+  public LoadRun keepAlive() {
+    return LoadRun.start(combined, (buffer, offset) -> 0, Pacing.closed(1), Idle.BACK_OFF);
   }
 
   /**
@@ -308,7 +335,7 @@ public final class FlowRun implements AutoCloseable {
     results.put("machine", HostInfo.describe());
     out.println(System.lineSeparator() + latencies);
     if (combined instanceof ResultCounts rejections) {
-      out.print(new Market(options.flow()).summarize(traders, results));
+      out.print(market().summarize(traders, results));
       out.println(rejections.summarize(results));
       reportEndedDays(results);
       out.println();

@@ -123,8 +123,7 @@ public final class LoadCommand implements Callable<Integer> {
       if (options.hasBooks()) {
         final Path party = identity.directory(cluster.config());
         final String account = party == null ? "" : TlsContext.of(party).own().name();
-        new Market(options.flow())
-            .define(run.connection().client(), Map.of(account, options.flow().limits()));
+        run.define(Map.of(account, options.flow().limits()));
         run.clearAccounts();
       } else {
         checkEcho(run.connection().client());

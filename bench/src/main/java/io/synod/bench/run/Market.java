@@ -37,9 +37,16 @@ public final class Market {
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final List<InstrumentSpec> instruments;
   private final OrderFlow flow;
+  private final Runnable beforeCall;
 
   public Market(final OrderFlow flow) {
+    this(flow, () -> {});
+  }
+
+  /** A blocking call polls only its own client, so the action must keep other sessions alive. */
+  Market(final OrderFlow flow, final Runnable beforeCall) {
     this.flow = flow;
+    this.beforeCall = beforeCall;
     instruments = flow.instruments();
   }
 
@@ -164,6 +171,7 @@ public final class Market {
   }
 
   private Reason call(final SynodClient client) {
+    beforeCall.run();
     final DirectBuffer reply = client.call(commands.buffer(), 0, commands.length(), TIMEOUT);
     if (reply.capacity() != Messages.HEADER_LENGTH + ResultDecoder.BLOCK_LENGTH
         || header.wrap(reply, 0).schemaId() != ResultDecoder.SCHEMA_ID
@@ -176,6 +184,7 @@ public final class Market {
   }
 
   private DirectBuffer query(final SynodClient client) {
+    beforeCall.run();
     return client.query(
         commands.buffer(), 0, commands.length(), ReadConsistency.LINEARIZABLE, TIMEOUT);
   }
