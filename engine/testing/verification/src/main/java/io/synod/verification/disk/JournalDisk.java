@@ -499,6 +499,11 @@ final class JournalDisk implements SimulatedDisk {
   }
 
   @Override
+  public boolean canRecordInstallation() {
+    return journal.canRecordInstallation();
+  }
+
+  @Override
   public long spareBytes() {
     return journal.spareBytes();
   }

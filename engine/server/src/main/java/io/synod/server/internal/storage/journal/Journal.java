@@ -325,7 +325,8 @@ public final class Journal implements LogStore, AutoCloseable {
   /**
    * {@inheritDoc}
    *
-   * @throws JournalException if there is no space for the record.
+   * @throws JournalException if there is no space for the record. {@link #canRecordInstallation}
+   *     tells that in advance.
    */
   @Override
   public void installed(final long instance) {
@@ -337,6 +338,12 @@ public final class Journal implements LogStore, AutoCloseable {
     chosenThrough(instance);
     appendMarker(InstalledEncoder.TEMPLATE_ID);
     state.installedThrough = instance;
+  }
+
+  /** An installation takes two markers, and a third if the snapshot has a newer configuration. */
+  @Override
+  public boolean canRecordInstallation() {
+    return preallocator.isReady() || appender.fitsMarkers(3);
   }
 
   @Override

@@ -40,6 +40,11 @@ public interface LogSpace {
    */
   default void recordChosen() {}
 
+  /** Whether the store has the space to record that a snapshot has replaced a part of the log. */
+  default boolean canRecordInstallation() {
+    return true;
+  }
+
   /** The number of bytes by which the store may still grow, if need be at the history's cost. */
   default long spareBytes() {
     return outOfSpaceReason().isEmpty() ? Long.MAX_VALUE : 0;

@@ -67,6 +67,11 @@ final class RecordAppender implements AutoCloseable {
             > appender.length();
   }
 
+  /** Whether this many records without a body fit into the segment. */
+  boolean fitsMarkers(final int count) {
+    return !isFull((count - 1) * (FRAME_LENGTH + RecordView.HEADER_LENGTH));
+  }
+
   /** Switches to an empty segment and appends its header record. */
   void begin(final SegmentAppender next) throws IOException {
     appender = next;

@@ -548,7 +548,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       if (!replica.prefix().lacks(instance)) {
         return compactor.needsSnapshot() || wantsCopy();
       }
-      return compactor.needsSnapshot() ? !saver.saveToFreeSpace() : loader.acceptsOffer(nowNs);
+      final boolean isUseful =
+          compactor.needsSnapshot() ? !saver.saveToFreeSpace() : loader.acceptsOffer(nowNs);
+      // While its disk is full, a node falls behind again after every installation.
+      return isUseful && store.canRecordInstallation();
     }
 
     @Override

@@ -223,6 +223,31 @@ class CompactionTest {
     awaitSpace();
   }
 
+  /** Each installation uses some of the space that the last segment keeps in reserve. */
+  @Test
+  @Tag("thorough")
+  void shouldDeclineSnapshotsThatAFullJournalCannotRecord() throws IOException {
+    start(SERVERS, 0, 1, 6);
+    truncations = through -> journal.truncate(0);
+    long newest = fill();
+    pass(LONG_NS);
+    while (replica.status().appliedThrough() == newest) {
+      newest += 1_000;
+      give(newest);
+      work(ofState);
+      pass(RETRY_NS);
+    }
+    assertFalse(journal.canRecordInstallation());
+
+    truncations = journal::truncate;
+    pass(LONG_NS);
+    work(ofFiles);
+    awaitSpace();
+    give(newest);
+    work(ofState);
+    assertEquals(newest, replica.status().appliedThrough());
+  }
+
   @Test
   void shouldFreeAFullJournalWithoutReplacingALiveState() {
     start(SERVERS, 0, 2, 6);
@@ -793,6 +818,11 @@ class CompactionTest {
     @Override
     public long maxBytes() {
       return journal.maxBytes() + extraJournalBytes;
+    }
+
+    @Override
+    public boolean canRecordInstallation() {
+      return journal.canRecordInstallation();
     }
 
     @Override
